@@ -39,8 +39,8 @@ export function loadOf(
   const { time } = trial.series;
   const loadedSpan = loadedSpanOf(scenario, trial, startUpSteps);
   const span = loadedSpan === undefined ? periodicSpan(scenario, time, startUpSteps) : loadedSpan;
-  const metrics = ratesOver(span, scenario, trial, counts);
   const shares = liveSharesOf(scenario, trial.series);
+  const metrics = ratesOver(span, shares, scenario, trial, counts);
   const liveShare = loadedSpan
     ? liveShareOver(loadedSpan, shares)
     : liveShareDuring(shares, (point) => bytesOver([point - 1, point], scenario, counts));
@@ -104,13 +104,13 @@ function loadedSpanOf(
 
 function ratesOver(
   span: Span | null,
+  shares: readonly number[],
   scenario: Scenario,
   trial: Trial,
   counts: TrialCounts,
 ): Metrics {
   const { time } = trial.series;
   const { streamRates = {}, named } = scenario.protocol.measures ?? {};
-  const shares = liveSharesOf(scenario, trial.series);
   const rate = (totalOver: (span: Span) => number, length: number): number | null =>
     span &&
     (length * totalOver(span)) / (time[span[1]]! - time[span[0]]!) / liveShareOver(span, shares);

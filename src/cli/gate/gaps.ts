@@ -33,20 +33,21 @@ export async function refusingGaps(
   const edits = changes.buildInputs(isBenchmarkOf(suite)).filter((file) => !BENCH_PART.test(file));
   if (edits.length === 0) return leftOut;
 
-  const files = new Set(fresh.map(({ file }) => file));
-  const others = suite.filter((file) => !files.has(file));
+  const byFile = Map.groupBy(fresh, ({ file }) => file);
+  const others = suite.filter((file) => !byFile.has(file));
   const command = commandText([...context.args, ...others.flatMap((file) => ["--suite", file])]);
   // Without isolation, a file that is named loses its guard.
   const mending = guarded.length > 0 ? "Mend it" : `Mend it, or name the other files: ${command}`;
   const missed = [...new Set(fresh.flatMap((gap) => gap.missed))];
   const advice = missed.length > 0 ? dataAdvice(missed, null, context) : mending;
-  const names = firstInWords([...files].map(shown));
+  const names = firstInWords([...byFile.keys()].map(shown));
   const need = `the change of ${firstInWords(edits)} cannot pass without a full run of ${names}`;
   context.stderr.write(`  ${printable(`${need}. ${advice}`)}\n`);
 
-  const refused = [...files].map((file): LeftOut => {
-    const { cause } = fresh.find((gap) => gap.file === file)!;
-    return { file, cause, isRefused: true };
-  });
-  return [...refused, ...leftOut.filter(({ file }) => !files.has(file))];
+  const refused = [...byFile].map(([file, [first]]): LeftOut => ({
+    file,
+    cause: first!.cause,
+    isRefused: true,
+  }));
+  return [...refused, ...leftOut.filter(({ file }) => !byFile.has(file))];
 }

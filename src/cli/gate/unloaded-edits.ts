@@ -46,7 +46,11 @@ export async function findUnloadedEdits(
   const changes = await changesIn(comparison);
   const isBench = isBenchmarkIn(comparison);
   const compared = targets.filter(({ known }) => known?.status === undefined);
-  const uses = usesOf(compared, changes, comparison);
+  const { root } = comparison.sides.head;
+  const uses = [
+    ...compared.flatMap(({ use }) => use ?? []),
+    ...simulations(comparison).map((args) => useOfSimulated(changes, root, args)),
+  ];
   const loaded = new Set(uses.flatMap((use) => [...use.loaded]));
   const inputs = changes.buildInputs(isBench);
   // AssemblyScript that is loaded as TypeScript may be the source of a module too.
@@ -86,15 +90,6 @@ export async function findUnloadedEdits(
     ...(isPartial && { isPartial }),
   };
   return { unloaded, unmeasured };
-}
-
-/** What these benchmarks load, and the scenarios and clusters. */
-function usesOf(targets: readonly Target[], changes: Changes, comparison: Comparison): FileUse[] {
-  const { root } = comparison.sides.head;
-  return [
-    ...targets.flatMap(({ use }) => use ?? []),
-    ...simulations(comparison).map((args) => useOfSimulated(changes, root, args)),
-  ];
 }
 
 function needsBuild(files: readonly string[], targets: readonly Target[]): NeedsBuild {
